@@ -255,14 +255,11 @@ test("a fault of applications needs three rounds too", () => {
   ]);
 });
 
-test("etcd needs no figure for brokers", () => {
-  const runs = RUNS.map((run) => ({
-    ...run,
-    samples: run.samples.filter(
-      ({ side, metric }) => side !== "etcd" || !metric.includes("broker"),
-    ),
-  }));
-  expect(resultsOf(runs).objections).toEqual([]);
+test("etcd needs no figure for the failover of brokers", () => {
+  const samples = runOf(tableOf("network")).samples.filter(
+    ({ side, metric }) => side !== "etcd" || !metric.includes("broker"),
+  );
+  expect(resultsOf(changed("network", { samples })).objections).toEqual([]);
 });
 
 test("a newer run replaces a whole table, so a peer from an older run does not fill its gap", () => {
