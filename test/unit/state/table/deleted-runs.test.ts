@@ -109,6 +109,18 @@ test.each([
   expect(budget.spent).toBeCloseTo(scanCost + (WorkCost.WINDOW * expected.versions) / 1024, 1);
 });
 
+test("a row with many versions is found from memory after the first search", () => {
+  const table = new SqlVersionedStore(new NodeSql());
+  for (let offset = 0; offset < 40; offset++) table.putAll(offset, [{ key: "k9", value: VALUE }]);
+  const store = new WriteBehindStore(table);
+  const firstFrom = (start: string) => store.scanFirst({ start, end: "l" }, 39);
+  const row = { key: "k9", offset: 39 };
+  expect(firstFrom("k1")).toMatchObject(row);
+  const reads = [vi.spyOn(table, "windowEnd"), vi.spyOn(table, "scan")];
+  expect(["k1", "k2", "k8"].map(firstFrom)).toMatchObject([row, row, row]);
+  expect(reads.map(({ mock }) => mock.calls.length)).toEqual([0, 0]);
+});
+
 test("scans find the rows that are written into such runs, or return with a truncation", async () => {
   const index = fc.nat({ max: KEYS });
   const step = fc.record({
