@@ -19,12 +19,11 @@ const MAX_LEFT_MS = 500;
 export const realTimers: Timers = {
   nowMs: readClock,
   after: (delayMs, run) => {
-    let isOff = false;
-    const timer = setTimeout(() => {
-      if (!isOff) run();
-    }, Math.ceil(delayMs));
+    // A timer that is left to expire must let go of `run`, which can refer to a large reply.
+    let callback: (() => void) | null = run;
+    const timer = setTimeout(() => callback?.(), Math.ceil(delayMs));
     return () => {
-      isOff = true;
+      callback = null;
       // The platform drops a request's timers at its end, which costs less than clearTimeout.
       if (delayMs > MAX_LEFT_MS) clearTimeout(timer);
     };

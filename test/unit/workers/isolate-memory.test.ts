@@ -1,8 +1,5 @@
 /** The limit on the sum of the caches of all controllers in an isolate. */
 
-import { setImmediate } from "node:timers/promises";
-import { setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
 import { afterEach, expect, test } from "vitest";
 import { BoundedCache } from "../../../src/base/bounded-cache.ts";
 import { observeCaches, STEP_BYTES } from "../../../src/base/cache-memory.ts";
@@ -12,6 +9,7 @@ import { MemoryBudget } from "../../../src/limits/memory-budget.ts";
 import { type Batch, readBatch } from "../../../src/protocol/record-batch.ts";
 import { LogTail } from "../../../src/raft/storage/log-tail.ts";
 import { cacheLimit, IsolateShares } from "../../../workers/controller/platform/isolate-memory.ts";
+import { isCollected } from "../../support/garbage.ts";
 import { dataBatch } from "../raft/lone-replica.ts";
 
 afterEach(() => observeCaches(null));
@@ -70,11 +68,7 @@ test("the tail of a log is cleared for another cache, and continues with the nex
 test("the limit does not keep the cache of an evicted object in memory", async () => {
   observeCaches(cacheLimit(10 * STEP_BYTES));
   const cache = new WeakRef(filled(4));
-  // A weak reference keeps its target until the current task ends.
-  await setImmediate();
-  setFlagsFromString("--expose-gc");
-  runInNewContext("gc")();
-  expect(cache.deref()).toBeUndefined();
+  expect(await isCollected(cache)).toBe(true);
 });
 
 test("a controller frees the buffers beyond its equal part when another controller of the isolate needs them", () => {

@@ -1,5 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { realTimers } from "../../../../workers/bindings/timers.ts";
+import { realTimers, withDeadline } from "../../../../workers/bindings/timers.ts";
+import { PendingReply } from "../../../../workers/gateway/quorum/pending-reply.ts";
+import { isCollected } from "../../../support/garbage.ts";
 
 beforeEach(() => {
   vi.useFakeTimers();
@@ -29,4 +31,24 @@ test.each([
   vi.advanceTimersByTime(2000);
   expect(run).not.toHaveBeenCalled();
   expect(vi.getTimerCount()).toBe(0);
+});
+
+test.each([
+  [
+    "a deadline",
+    (reply) => withDeadline(realTimers, 500, Promise.resolve(reply)).then(() => undefined),
+  ],
+  [
+    "an attempt",
+    (reply) => {
+      const pending = new PendingReply(realTimers);
+      pending.after(500, () => pending.end(null));
+      pending.end(reply);
+    },
+  ],
+])("the cancelled timer of %s does not keep the reply in memory", async (_, receive) => {
+  const reply = new WeakRef({ kind: "read" });
+  await receive(reply.deref());
+  expect(await isCollected(reply)).toBe(true);
+  expect(vi.getTimerCount()).toBe(1);
 });

@@ -1,13 +1,12 @@
 /** Mutation quotas: the token buckets of clients and their throttle times. */
 
-import { setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
 import { describe, expect, it } from "vitest";
 import {
   MutationQuotas,
   QuotaUsage,
   UNLIMITED,
 } from "../../../../src/state/quotas/mutation-quota.ts";
+import { collectGarbage } from "../../../support/garbage.ts";
 import { clusterState } from "../cluster-state.ts";
 import { record, type StateUnderTest } from "../records.ts";
 
@@ -30,8 +29,7 @@ function everybodyHasOne(): StateUnderTest {
 
 /** The heap in use after a garbage collection. */
 function heapBytes(): number {
-  setFlagsFromString("--expose-gc");
-  (runInNewContext("gc") as () => void)();
+  collectGarbage();
   return process.memoryUsage().heapUsed;
 }
 
