@@ -4,6 +4,7 @@
  */
 
 import { test } from "vitest";
+import { untilPreferredLeads } from "../support/preferred-leader.ts";
 import { hostedCluster } from "./hosted-cluster.ts";
 
 test.for([3, 1])(
@@ -14,6 +15,7 @@ test.for([3, 1])(
     const { client } = cluster;
     const [silence] = await Promise.all([101, 102, 103].map(cluster.runHttpBroker));
     const readEpoch = async () => (await client.quorum.get()).value.leader_epoch;
+    await untilPreferredLeads(client);
     const firstEpoch = await readEpoch();
     await cluster.createTopics(15, 3000);
     const { voters } = (await client.quorum.verify()).value;

@@ -12,6 +12,7 @@ import { promisify } from "node:util";
 import { describe, expect, type TestContext, test } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import { SIZE } from "../../../src/limits/limits.ts";
+import { untilPreferredLeads } from "../../support/preferred-leader.ts";
 import { startBrokers } from "./brokers.ts";
 import { HOSTS, type HostedQuorum, ISOLATE_BYTES } from "./hosts.ts";
 import type { CacheReport } from "./run-caches.ts";
@@ -49,6 +50,7 @@ async function unharmed<T>(
     epoch: (await admin.quorum.get()).value.leader_epoch,
     fencings: count("broker-fenced"),
   });
+  await untilPreferredLeads(admin);
   const before = await readHarm();
   const startMs = performance.now();
   const result = load();
