@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import type { ApiReply } from "../../../../src/controller/node/call-table.ts";
 import { realTimers, withDeadline } from "../../../../workers/bindings/timers.ts";
 import { PendingReply } from "../../../../workers/gateway/quorum/pending-reply.ts";
 import { isCollected } from "../../../support/garbage.ts";
@@ -36,19 +37,20 @@ test.each([
 test.each([
   [
     "a deadline",
-    (reply) => withDeadline(realTimers, 500, Promise.resolve(reply)).then(() => undefined),
+    (reply: ApiReply) =>
+      withDeadline(realTimers, 500, Promise.resolve(reply)).then(() => undefined),
   ],
   [
     "an attempt",
-    (reply) => {
+    (reply: ApiReply) => {
       const pending = new PendingReply(realTimers);
       pending.after(500, () => pending.end(null));
       pending.end(reply);
     },
   ],
 ])("the cancelled timer of %s does not keep the reply in memory", async (_, receive) => {
-  const reply = new WeakRef({ kind: "read" });
-  await receive(reply.deref());
+  const reply = new WeakRef({} as ApiReply);
+  await receive(reply.deref()!);
   expect(await isCollected(reply)).toBe(true);
   expect(vi.getTimerCount()).toBe(1);
 });
