@@ -16,7 +16,8 @@ import { REGIONS_TABLE } from "../regions/results.ts";
 import { markerOf, ORIGIN, type RunFile, resultsOf, withResults } from "./page.ts";
 import { PAGE_TABLES } from "./tables.ts";
 
-const textOf = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
+const urlOf = (path: string) => new URL(`../../../${path}`, import.meta.url);
+const textOf = (path: string) => readFileSync(urlOf(path), "utf8");
 const PAGE = textOf("docs/reference/performance.md");
 const README = textOf("README.md");
 const NAMES = [ORIGIN, ...PAGE_TABLES.map((spec) => spec.case)];
@@ -200,6 +201,18 @@ test("a table from another machine is named with that machine", () => {
   ]);
 });
 
+test.each([
+  [{ cpu: "another CPU" }, "2 cores (another CPU) with 8 GiB of memory, Linux 7.0 and Node v22"],
+  [{ memoryGib: 9 }, "2 cores (a CPU) with 9 GiB of memory, Linux 7.0 and Node v22"],
+  [{ kernel: "8" }, "2 cores (a CPU) with 8 GiB of memory, Linux 8 and Node v22"],
+  [{ node: "v26" }, "2 cores (a CPU) with 8 GiB of memory, Linux 7.0 and Node v26"],
+])("a machine that differs only in %j is another machine", (change, machine) => {
+  const { paragraphs } = resultsOf(changed("network", { machine: { ...MACHINE, ...change } }));
+  expect(paragraphs.get(ORIGIN)?.split("\n").slice(2)).toEqual([
+    `- ${machine}: *With a round trip between the controllers*`,
+  ]);
+});
+
 test("figures for another release of Apache are refused", () => {
   expect(() => resultsOf(changed("network", { apacheVersion: "4.3.1" }))).toThrow(
     `network.json was not measured against Apache Kafka ${NEWEST_VERSION}.`,
@@ -217,15 +230,49 @@ test("uncommitted changes, a small run and a missing benchmark are objections", 
   ]);
 });
 
-test("the command writes nothing if it has an objection", () => {
+/** Reports a process's writes as lines of JSON. The command itself uses stdout and stderr. */
+const REPORT_WRITES = `
+  import fs from "node:fs";
+  import { syncBuiltinESMExports } from "node:module";
+  fs.writeFileSync = (path, text) => fs.writeSync(3, JSON.stringify([String(path), text]) + "\\n");
+  syncBuiltinESMExports();
+`;
+
+/** Runs the command. `writes` has the URL and the text of each file that it would write. */
+function runCommand(runs: readonly RunFile[]) {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bench-document-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const path = join(folder, "run.json");
-  writeFileSync(path, JSON.stringify({ ...ADMIN, missing: [] }));
+  const paths = runs.map((run) => {
+    const path = join(folder, run.path);
+    writeFileSync(path, JSON.stringify({ ...run, missing: [] }));
+    return path;
+  });
   // Without permission to write, a faulty command cannot overwrite the real page.
   const flags = ["--no-warnings", "--permission", "--allow-fs-read=*"];
-  const command = [...flags, join(import.meta.dirname, "main.ts"), path];
-  const { status, stderr } = spawnSync(process.execPath, command, { encoding: "utf8" });
+  const preload = `--import=data:text/javascript,${encodeURIComponent(REPORT_WRITES)}`;
+  const command = [...flags, preload, join(import.meta.dirname, "main.ts"), ...paths];
+  const { status, stderr, output } = spawnSync(process.execPath, command, {
+    encoding: "utf8",
+    stdio: ["ignore", "ignore", "pipe", "pipe"],
+  });
+  const lines = output[3]!.split("\n").slice(0, -1);
+  return { status, stderr, writes: lines.map((line): unknown => JSON.parse(line)) };
+}
+
+test("the command writes the new figures into both the page and the README", () => {
+  const page = withResults(PAGE, resultsOf(RUNS));
+  expect(runCommand(RUNS)).toEqual({
+    status: 0,
+    stderr: "",
+    writes: [
+      [urlOf("docs/reference/performance.md").href, page],
+      [urlOf("README.md").href, withMeasuredResults(README, page)],
+    ],
+  });
+});
+
+test("the command writes nothing if it has an objection", () => {
+  const { status, stderr, writes } = runCommand([ADMIN]);
   expect(stderr.trim().split("\n  ")).toEqual([
     "Nothing was written:",
     "No file has results of broker-calls.",
@@ -235,7 +282,7 @@ test("the command writes nothing if it has an objection", () => {
     "No file has results of most-partitions.",
     "No file has results of writer-wait.",
   ]);
-  expect(status).toBe(1);
+  expect([status, writes]).toEqual([1, []]);
 });
 
 test("two rounds are too few", () => {
