@@ -3,7 +3,7 @@ import { waitUntil } from "../harness/kafka/deadline.ts";
 
 /**
  * Any voter can win a new cluster's first election, and hands over to the preferred one about 10 s
- * later. A test that counts elections must begin after that.
+ * later. A test that counts elections, or keeps calling one leader, must begin after that.
  */
 export async function untilPreferredLeads(client: QuorateClient): Promise<void> {
   await waitUntil("the preferred voter leads", 120_000, async () => {

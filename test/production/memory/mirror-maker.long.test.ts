@@ -11,6 +11,7 @@ import { activeMember } from "../../harness/side/kafka-side.ts";
 import { quorumIn } from "../../harness/stock/deployed-quorum.ts";
 import { createAbsentTopics, joinAbsentBroker } from "../../support/absent-broker.ts";
 import { MIRRORED, mirroredAcls, mirroredConfigs } from "../../support/mirror-requests.ts";
+import { untilPreferredLeads } from "../../support/preferred-leader.ts";
 import { enveloped } from "../../unit/controller/kafka/requests.ts";
 import { errorCounts, many } from "../../unit/controller/tenant-cluster.ts";
 import { HOSTED_MEMORY_MB, underLimit } from "./under-limit.ts";
@@ -57,6 +58,8 @@ test(
         AUTHORIZER,
       );
       context.onTestFinished(() => quorum.close());
+      const client = isolate.clientOf(quorum.http?.token);
+      await untilPreferredLeads(client);
       const { port } = await activeMember(quorum);
       const controller = await KafkaClient.open(port);
       await joinAbsentBroker(controller, quorum.clusterId, { name: "PLAINTEXT", port: 9092 });
@@ -78,7 +81,6 @@ test(
       expect(await syncConfigs("1000")).toEqual({ NONE: MIRRORED.topics });
       expect(await syncAcls(1)).toEqual({ NONE: MIRRORED.acls - 1 });
 
-      const client = isolate.clientOf(quorum.http?.token);
       /** For the configs and for the ACLs, whether the last sync has taken effect. */
       const effects = async () => [
         (await client.topicConfigs.get(last, "retention.ms")).value.value === "2000",
