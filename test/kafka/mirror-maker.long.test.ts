@@ -6,6 +6,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { QuorateClient } from "../../client/quorate-client.ts";
 import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { freePorts } from "../../host/ports.ts";
 import { ErrorCode } from "../../src/base/error-code.ts";
@@ -29,6 +30,7 @@ import { activeMember } from "../harness/side/kafka-side.ts";
 import { startUnderMiniflare } from "../harness/stock/deployed-quorum.ts";
 import { createAbsentTopics, joinAbsentBroker } from "../support/absent-broker.ts";
 import { MIRRORED, mirroredAcls, mirroredConfigs } from "../support/mirror-requests.ts";
+import { untilPreferredLeads } from "../support/preferred-leader.ts";
 import { altering, describing, errorCounts, many } from "../unit/controller/tenant-cluster.ts";
 import { acl, aclFilter } from "../unit/state/acls/acls.ts";
 
@@ -54,6 +56,7 @@ const HOSTS = {
   async "in the Worker"(folder: string, release: string) {
     const quorum = await startUnderMiniflare({ folder, release, properties: PROPERTIES });
     onTestFinished(() => quorum.close());
+    await untilPreferredLeads(new QuorateClient(quorum.http!));
     const { clusterId, lines, ports } = quorum;
     const controllers = ports.map((port) => `127.0.0.1:${port}`).join();
     return { clusterId, controllers, port: (await activeMember(quorum)).port, lines };
